@@ -16,10 +16,10 @@ use ccm_core::value::{Map, Value};
 use ccm_core::{Error, Result};
 use nix::unistd::syncfs;
 use rustix::fs::{FlockOperation, flock};
-use sha2::{Digest, Sha256};
 
 use crate::files::flush_renames;
 use crate::os::errno::io_fault;
+use crate::sha256::Sha256;
 use crate::source::Loaded;
 use crate::trusted;
 use crate::unpack::{Unpacked, discard};

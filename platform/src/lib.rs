@@ -53,6 +53,7 @@ mod process;
 mod reader;
 pub mod remote;
 pub mod root;
+mod sha256;
 pub mod site;
 pub mod source;
 pub mod state;

@@ -3,7 +3,7 @@
 //! Each type that is used as `dyn Read` gets its own copy of `read_to_end` and the other provided
 //! methods, about 1 KB of code. Readers that are wrapped in [`Reader`] share one copy.
 
-use std::io::{Read, Result};
+use std::io::{BufReader, Read, Result};
 
 /// A reader of any type.
 pub(crate) struct Reader<'a>(Box<ReadFn<'a>>);
@@ -13,6 +13,11 @@ type ReadFn<'a> = dyn FnMut(&mut [u8]) -> Result<usize> + 'a;
 impl<'a> Reader<'a> {
     pub(crate) fn new(mut inner: impl Read + 'a) -> Self {
         Self::from_fn(move |buffer| inner.read(buffer))
+    }
+
+    /// A reader that makes few reads of `inner`, each of which may poll for signals.
+    pub(crate) fn buffered(inner: impl Read + 'a) -> Self {
+        Self::new(BufReader::with_capacity(32 << 10, Self::new(inner)))
     }
 
     /// A reader whose [`Read::read`] is this function.

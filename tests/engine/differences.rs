@@ -22,8 +22,14 @@ impl Observer for Listed {
         );
         let each = event.differences().iter().map(|delta| {
             let mut words = vec![delta.action.to_owned(), delta.what.clone()];
-            words.extend(delta.from.iter().map(|from| format!("from {from}")));
-            words.extend(delta.to.iter().map(|to| format!("to {to}")));
+            words.extend(
+                delta
+                    .details()
+                    .from
+                    .iter()
+                    .map(|from| format!("from {from}")),
+            );
+            words.extend(delta.details().to.iter().map(|to| format!("to {to}")));
             words.extend(
                 delta
                     .because

@@ -103,11 +103,12 @@ systems:
                            the tests of other processors, with qemu's user emulation
 
 benchmarks:
-  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --first-run | --capture | --transfers [--old BIN]] [--ccm BIN]
+  bench [--count | --linear | --network [--faults] | --site | --ssh | --publish | --tarball | --copy | --overlay [--old BIN] [--folder DIR] | --first-run | --capture | --transfers [--old BIN]] [--ccm BIN]
                            time and memory; instructions of each language; a search for quadratic code;
                            downloads, and servers that fail; a whole machine, beside a shell script;
                            --host, beside plain logins; mesh publish of 50 and 500 machines;
                            local tarballs of 30 and 300 MiB; the wear of a copied directory, beside rsync;
+                           a root overlay from a tarball and a bundle, beside tar and rsync;
                            flushes, bytes and time of a first run, beside CFEngine and rsync;
                            the upload of ccm and a large object, beside the last release
   compare [--ccm BIN] [--reference BIN]

@@ -7,6 +7,7 @@ use ccm_core::engine::Loaded;
 use ccm_core::engine::check::Check;
 use ccm_core::host::{Accounts, FileKind, Files, Stat};
 use ccm_core::manifest::SecretFile;
+use ccm_core::resource::real_path;
 use ccm_core::resource::setuid::is_closed;
 use ccm_core::span::Source;
 use ccm_core::text::path;
@@ -24,7 +25,8 @@ pub(crate) struct Cache(RefCell<NameMap<Result<Source>>>);
 
 impl Cache {
     /// Loads the secret files of a manifest. With a `check`, files that cannot be decrypted, or that
-    /// may be missing because git ignores them or only a device has them, are listed as not checked instead of failing.
+    /// may be missing because git ignores them or only a device has them, are listed as not checked
+    /// instead of failing.
     pub(crate) fn load(
         &self,
         manifest: &Loaded,
@@ -118,8 +120,11 @@ fn require_protected(file: &str, host: &Linux) -> Result<()> {
         }
     };
     // A missing file is reported when it is read.
-    let real = std::fs::canonicalize(file).unwrap_or_default();
-    for path in Path::new(file).ancestors().chain(real.ancestors()) {
+    let real = real_path(file, host).unwrap_or_default();
+    for path in Path::new(file)
+        .ancestors()
+        .chain(Path::new(&real).ancestors())
+    {
         let path = path.to_string_lossy();
         if !path.is_empty() && host.stat(&path)?.is_some_and(is_open) {
             return Err(Error::invalid(format!(

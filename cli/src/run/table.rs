@@ -101,6 +101,7 @@ impl<'a> Table<'a> {
         let has_uncertain_causes = match event.differences() {
             _ if event.kind.name == "apply" => has_no_certain_child,
             [only] => only
+                .details()
                 .because
                 .as_ref()
                 .is_some_and(|causes| !causes.is_empty() && causes.iter().all(is_uncertain)),
@@ -362,12 +363,16 @@ fn phrase(delta: &Delta, noop: bool) -> String {
         verb => past(verb),
     };
     let mut words = vec![&*verb, &delta.what];
-    for (at, value) in [&delta.from, &delta.to].into_iter().flatten().enumerate() {
+    for (at, value) in [&delta.details().from, &delta.details().to]
+        .into_iter()
+        .flatten()
+        .enumerate()
+    {
         words.push(if at > 0 { "→" } else { "" });
         words.push(if value.is_empty() { "(none)" } else { value });
     }
     let changed = if noop { WOULD_CHANGE } else { "changed" };
-    let reason = match delta.because.as_deref() {
+    let reason = match delta.details().because.as_deref() {
         None => String::new(),
         Some([]) => "because of a change in an earlier run".into(),
         Some([one]) => format!("because {one} {changed}"),

@@ -3,6 +3,7 @@
 //! Each type fills the list in [`super::Resource::deltas`]. Secret properties are listed by name
 //! only, never with their values.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -20,6 +21,13 @@ pub struct Delta {
     pub action: &'static str,
     /// The property, key or file; empty for the resource as a whole.
     pub what: String,
+    /// Boxed, since each of the many paths of a copy has none.
+    details: Option<Box<DeltaDetails>>,
+}
+
+/// What is known of a [`Delta`] besides its name.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DeltaDetails {
     /// The old value, if it is known and not a secret.
     pub from: Option<String>,
     /// The new value, if it is known and not a secret.
@@ -28,18 +36,31 @@ pub struct Delta {
     pub because: Option<Vec<String>>,
 }
 
+impl Delta {
+    /// The values and the causes.
+    #[must_use]
+    pub fn details(&self) -> &DeltaDetails {
+        static NONE: DeltaDetails = DeltaDetails {
+            from: None,
+            to: None,
+            because: None,
+        };
+        self.details.as_deref().unwrap_or(&NONE)
+    }
+}
+
 impl Serialize for Delta {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("action", self.action)?;
         let what = Some(&self.what).filter(|what| !what.is_empty());
-        let (from, to) = (self.from.as_ref(), self.to.as_ref());
-        for (key, text) in [("what", what), ("from", from), ("to", to)] {
+        let DeltaDetails { from, to, because } = self.details();
+        for (key, text) in [("what", what), ("from", from.as_ref()), ("to", to.as_ref())] {
             if let Some(text) = text {
                 map.serialize_entry(key, text)?;
             }
         }
-        if let Some(because) = &self.because {
+        if let Some(because) = because {
             map.serialize_entry("because", because)?;
         }
         map.end()
@@ -77,12 +98,15 @@ impl Deltas {
         from: Option<&str>,
         to: Option<&str>,
     ) {
-        self.0.push(Delta {
-            action,
-            what: what.into(),
+        let details = || DeltaDetails {
             from: from.map(Into::into),
             to: to.map(Into::into),
             because: None,
+        };
+        self.0.push(Delta {
+            action,
+            what: what.into(),
+            details: from.or(to).map(|_| Box::new(details())),
         });
     }
 
@@ -120,7 +144,7 @@ impl Deltas {
     /// Records which changed resources triggered the refresh, which is the first action.
     pub(crate) fn explain(&mut self, changed: Vec<String>) {
         if let Some(refresh) = self.0.first_mut() {
-            refresh.because = Some(changed);
+            refresh.details.get_or_insert_default().because = Some(changed);
         }
     }
 
@@ -132,11 +156,14 @@ impl Deltas {
                 .is_some_and(|text| private.hide(text) != **text)
         };
         for delta in &mut self.0 {
-            if has_secret(&delta.from) || has_secret(&delta.to) {
-                (delta.from, delta.to) = (None, None);
-            }
             delta.what = private.hide(&delta.what).into_owned();
-            for cause in delta.because.iter_mut().flatten() {
+            let Some(details) = &mut delta.details else {
+                continue;
+            };
+            if has_secret(&details.from) || has_secret(&details.to) {
+                (details.from, details.to) = (None, None);
+            }
+            for cause in details.because.iter_mut().flatten() {
                 if let Some(reference) = Reference::parse(cause.as_str()) {
                     *cause = reference.without(private).as_str().into();
                 }

@@ -19,7 +19,9 @@ use super::types::exec::Exec;
 use super::types::file::{File, Source, list_source};
 use super::types::line::Line;
 use super::undo::Stored;
-use super::{Common, Deltas, Planned, Ready, Reference, Resource, RunCache, TYPES, Type, contents};
+use super::{
+    Common, Delta, Deltas, Planned, Ready, Reference, Resource, RunCache, TYPES, Type, contents,
+};
 use crate::error::Lint;
 use crate::host::{Files, Host};
 use crate::parts::WRITES_FILES;
@@ -51,12 +53,31 @@ pub(crate) fn keys(
         &resource.common,
         target.and_then(Option::as_deref),
     );
-    let mut keys = editor.keys(&mut deltas.0.iter().map(|delta| (delta.action, &*delta.what)));
-    if editor.is_directory() && !keys.is_empty() {
-        keep_followed(&mut keys, resource, cache, host);
+    let keys_of = |deltas: &[Delta]| {
+        editor.keys(&mut deltas.iter().map(|delta| (delta.action, &*delta.what)))
+    };
+    if !editor.is_directory() {
+        return keys_of(&deltas.0);
     }
-    keys
+    // The keys of a large copy would not fit into memory all at once.
+    let (mut all, mut seen) = (Vec::new(), NameSet::default());
+    for mut keys in deltas
+        .0
+        .chunks(CHUNK)
+        .map(keys_of)
+        .filter(|keys| !keys.is_empty())
+    {
+        keep_followed(&mut keys, resource, cache, host);
+        all.extend(
+            keys.into_iter()
+                .filter(|key| seen.insert(key.as_str().into())),
+        );
+    }
+    all
 }
+
+/// The number of differences whose keys are built together.
+const CHUNK: usize = 512;
 
 /// Drops the keys of a copy that no subscription needs, since a copy may change thousands of paths.
 ///

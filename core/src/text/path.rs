@@ -7,6 +7,9 @@ use alloc::vec::Vec;
 /// after a name. An empty path becomes `.`. As Go's `path.Clean`.
 #[must_use]
 pub fn clean(path: &str) -> String {
+    if is_plain(path) {
+        return path.into();
+    }
     let rooted = path.starts_with('/');
     let mut kept: Vec<&str> = Vec::new();
     for part in path.split('/') {
@@ -35,6 +38,18 @@ pub fn clean(path: &str) -> String {
     clean
 }
 
+/// Whether no part of a path is empty or starts with a dot. Most paths are so, and are clean.
+fn is_plain(path: &str) -> bool {
+    let mut previous = b'/';
+    for &byte in path.strip_prefix('/').unwrap_or(path).as_bytes() {
+        if previous == b'/' && matches!(byte, b'/' | b'.') {
+            return false;
+        }
+        previous = byte;
+    }
+    previous != b'/'
+}
+
 /// Whether [`clean`] would return the same path.
 #[must_use]
 pub fn is_clean(path: &str) -> bool {
@@ -58,14 +73,14 @@ pub fn is_clean(path: &str) -> bool {
 /// A part that begins with `/` does not start at the root again. As Go's `path.Join`.
 #[must_use]
 pub fn join(parts: &[&str]) -> String {
-    let mut joined = String::new();
+    let mut joined = String::with_capacity(parts.iter().map(|part| part.len() + 1).sum());
     for part in parts.iter().filter(|part| !part.is_empty()) {
-        if !joined.is_empty() {
+        if !joined.is_empty() && !joined.ends_with('/') {
             joined.push('/');
         }
         joined.push_str(part);
     }
-    if joined.is_empty() {
+    if joined.is_empty() || is_plain(&joined) {
         joined
     } else {
         clean(&joined)

@@ -11,13 +11,13 @@ use ccm_core::text::modes::{STICKY, UsualMode};
 use ccm_core::text::path;
 use ccm_core::value::NameMap;
 use ccm_core::{Error, Result};
-use sha2::{Digest, Sha256};
 
 use super::index::{Entry, Index, MANIFEST};
 use super::modes::{self, Modes};
 use super::{BLOCK, INDEX, SIGNATURE, Seal, SecretKey, headers};
 use crate::open::open_regular;
 use crate::os::errno::io_fault;
+use crate::sha256::Sha256;
 use crate::site::{Content, Site};
 
 /// The members of a bundle. Files are read once for their digests, and again when they are written.
@@ -194,7 +194,7 @@ fn copy(content: &Content, to: &mut dyn Write) -> Result<(u64, [u8; 32])> {
         Content::File(path) => std::io::copy(&mut open_regular(path)?.0, &mut summing)
             .map_err(|error| io_fault("copy", &**path, &error))?,
     };
-    Ok((size, summing.sum.finalize().into()))
+    Ok((size, summing.sum.finalize()))
 }
 
 struct Summing<'a> {

@@ -23,12 +23,12 @@ use std::io::{Read, Write};
 use ccm_core::error::Kind;
 use ccm_core::host::{Files, Processes};
 use ccm_core::{Error, Result};
-use sha2::{Digest, Sha256};
 
 use self::headers::{header, headers};
 use self::index::{Entry, Index};
 use self::minisign::Signature;
 use crate::os::errno::io_fault;
+use crate::sha256::Sha256;
 use crate::unpack::Unpacked;
 use crate::unpack::member::Tree;
 use crate::{Linux, read_up_to, trusted};
@@ -335,12 +335,12 @@ impl Stream<'_> {
                 .min(usize::try_from(left).unwrap_or(usize::MAX));
             let piece = &mut buffer[..piece];
             self.exactly(piece)?;
-            sum.update(&*piece);
+            sum.update(piece);
             to.write_all(piece)
                 .map_err(|error| io_fault("write", &*entry.path, &error))?;
             left -= piece.len() as u64;
         }
-        if entry.link.is_none() && sum.finalize()[..] != entry.digest {
+        if entry.link.is_none() && sum.finalize() != entry.digest {
             return Err(Error::invalid(format!(
                 "{} differs from what was signed",
                 entry.path

@@ -9,7 +9,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 use ccm_core::text::address::{SENT, SENT_WHOLE, looks_partly_sent};
-use ccm_core::text::site_links;
+use ccm_core::text::{path, site_links};
 use ccm_core::value::NameSet;
 use ccm_core::{Error, Result};
 
@@ -25,6 +25,32 @@ struct Site {
     top: String,
     /// The names of the symlinks, relative to `top`.
     links: NameSet,
+    /// The last components of those names. A path without one of them meets no symlink.
+    ends: NameSet,
+    /// The latest folder that was found to have none of them, since a copy asks for each file.
+    clear: RefCell<String>,
+}
+
+impl Site {
+    /// Whether a symlink may be on a path, which is relative to `top`.
+    fn may_have_link(&self, name: &str) -> bool {
+        if self.ends.is_empty() {
+            return false;
+        }
+        let mut clear = self.clear.borrow_mut();
+        let rest = name.strip_prefix(&**clear);
+        let rest = rest.filter(|rest| rest.is_empty() || rest.starts_with('/'));
+        let mut parts = rest.unwrap_or(name).split('/');
+        if parts.any(|part| !part.is_empty() && self.ends.contains(part)) {
+            return true;
+        }
+        if let Some((folder, last)) = name.rsplit_once('/')
+            && rest.is_none_or(|rest| rest.len() > last.len() + 1)
+        {
+            folder.clone_into(&mut clear);
+        }
+        false
+    }
 }
 
 impl Linux {
@@ -35,9 +61,12 @@ impl Linux {
         let mut sites = self.confined.0.borrow_mut();
         // The agent unpacks many sites during its life.
         sites.retain(|site| site.top != top && Path::new(&site.top).exists());
-        let mut names = NameSet::default();
-        links.iter().for_each(|link| names.add(link));
-        sites.push(Site { top, links: names });
+        sites.push(Site {
+            top,
+            clear: RefCell::default(),
+            links: links.iter().map(|link| link.as_str().into()).collect(),
+            ends: links.iter().map(|link| path::name(link).into()).collect(),
+        });
     }
 
     /// As [`Linux::confine`], for all symlinks of a site in which no command has run yet.
@@ -63,6 +92,15 @@ impl Confined {
         self.top_of(folder).is_some()
     }
 
+    /// Whether a path is in the private folder of a site, which no other user can enter.
+    pub(super) fn is_private(&self, path: &str) -> bool {
+        let is_inside = |site: &Site| {
+            path.strip_prefix(&site.top)
+                .is_some_and(|it| !it.contains(".."))
+        };
+        self.0.borrow().iter().any(is_inside)
+    }
+
     /// The top of the site that has a folder.
     pub(super) fn top_of(&self, folder: &str) -> Option<String> {
         if let Some(start) = folder.find(SENT) {
@@ -76,8 +114,9 @@ impl Confined {
     /// Fails if a symlink on `path`, or at its end, leads out of its site, or to a part of the
     /// sender's files that the site lacks.
     pub(crate) fn check(&self, path: &str) -> Result<()> {
-        for Site { top, links } in self.0.borrow().iter() {
-            let Some(name) = path.strip_prefix(top).filter(|_| !links.is_empty()) else {
+        for site @ Site { top, links, .. } in self.0.borrow().iter() {
+            let name = path.strip_prefix(top);
+            let Some(name) = name.filter(|name| site.may_have_link(name)) else {
                 continue;
             };
             let mut dangling = None;

@@ -46,11 +46,11 @@ use ccm_core::{Error, Result};
 use nix::errno::Errno;
 use nix::fcntl::OFlag;
 use nix::sys::stat::{Mode, umask};
-use sha2::{Digest, Sha256};
 
 use crate::bundle::{PATTERNS_FILE, sent_patterns};
 use crate::os::errno::{fault, io_fault};
 use crate::os::wide::{self, FileStat, lstat, stat, statvfs};
+use crate::sha256::Sha256;
 use crate::unpack::{self, PrivateFolder};
 use crate::{Linux, open, read_up_to, trusted};
 
@@ -86,7 +86,9 @@ pub(crate) use confined::Confined;
 pub(crate) use fat::OldFile;
 pub(crate) use labels::Labels;
 pub(crate) use learned::Learned;
-pub(crate) use remove::{directory as remove_directory, empty as empty_directory};
+pub(crate) use remove::{
+    directory as remove_directory, empty as empty_directory, private as remove_private,
+};
 pub(crate) use staging::Staging;
 pub(crate) use target::flush_renames;
 
@@ -483,10 +485,23 @@ impl Linux {
         self.accounts.doubt_after(path);
     }
 
+    /// As [`open::open_examined`]. In an unpacked site nobody can plant a link, so an old kernel need
+    /// not open each component of the path.
+    fn open_source(&self, path: &str) -> Result<(File, FileStat)> {
+        if self.confined.is_private(path)
+            && let Ok(file) = open_to_compare(path)
+            && let Ok(status) = wide::fstat(&file)
+            && kind(&status) == FileKind::Regular
+        {
+            return Ok((file.into(), status));
+        }
+        open::open_examined(path)
+    }
+
     /// Whether an open file has the same content as the regular file at `other`.
     fn has_content_of(&self, file: &OwnedFd, path: &str, other: &str) -> Result<bool> {
         let fail = |error| io_fault("read", other, &error);
-        let (mut other_file, status) = open::open_examined(other)?;
+        let (mut other_file, status) = self.open_source(other)?;
         let mut ours = self.scratch.borrow_mut();
         let (mut theirs, mut compared) = (Vec::new(), 0);
         loop {
@@ -495,7 +510,9 @@ impl Linux {
                 Ok(0) => return Ok(other_file.read(&mut ours).map_err(fail)? == 0),
                 read => read.map_err(|errno| fault("read", path, errno))?,
             };
-            theirs.resize(count, 0);
+            if theirs.len() != count {
+                theirs = vec![0; count];
+            }
             match other_file.read_exact(&mut theirs) {
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(false),
                 read => read.map_err(fail)?,

@@ -194,6 +194,15 @@ pub(crate) fn empty(parent: &OwnedFd, directory: &OwnedFd, path: &str) -> Result
     scope.walk(directory, path, MAX_DEPTH, Pass::Remove)
 }
 
+/// Removes a private folder of ccm in one pass, up to the first thing that must not be removed.
+pub(crate) fn private(path: &str) -> Result<()> {
+    let target = Target::of(path)?;
+    let directory = openat(&target.directory, target.name, DIRECTORY, Mode::empty());
+    let directory = directory.map_err(|errno| fault("remove", path, errno))?;
+    Scope::around(&target.directory, path)?.walk(&directory, path, MAX_DEPTH, Pass::Remove)?;
+    unlink(&target, UnlinkatFlags::RemoveDir, false)
+}
+
 pub(super) const DIRECTORY: OFlag = OFlag::O_DIRECTORY
     .union(OFlag::O_NOFOLLOW)
     .union(OFlag::O_CLOEXEC);
@@ -239,6 +248,13 @@ impl Scope {
             let entry = entry.map_err(fail)?;
             let name = entry.file_name();
             if matches!(name.to_bytes(), b"." | b"..") {
+                continue;
+            }
+            // The kernel itself refuses to unlink a file that is a mount point.
+            if pass == Pass::Remove
+                && entry.file_type() == rustix::fs::FileType::RegularFile
+                && unlinkat(directory, name, UnlinkatFlags::NoRemoveDir).is_ok()
+            {
                 continue;
             }
             let path = format!("{path}/{}", name.to_string_lossy());

@@ -9,9 +9,9 @@ use ccm_core::remote::{PIECE, is_static, target_of};
 use ccm_core::text::hex;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use sha2::{Digest, Sha256};
 
 use crate::os::errno::io_fault;
+use crate::sha256::Sha256;
 use crate::{environment, read_up_to};
 
 const OWN: &str = "/proc/self/exe";

@@ -12,7 +12,6 @@ use ccm_core::text::address::is_remote;
 use ccm_core::text::hex;
 use ccm_core::text::secret::hide_user_info;
 use ccm_core::{Error, Result};
-use sha2::{Digest, Sha256};
 
 use super::address::Address;
 use super::input::Input;
@@ -21,6 +20,7 @@ use crate::open::open_regular;
 use crate::os::clock::uptime;
 use crate::os::errno::{io_fault, is_missing};
 use crate::reader::Reader;
+use crate::sha256::Sha256;
 use crate::{Linux, state};
 
 /// The cache of versions and digests of files on servers.
@@ -86,9 +86,10 @@ impl Servers {
 /// The cache key of a download. It includes the headers, since a header such as `Accept` can select
 /// another file at the same address.
 fn key(address: &str, headers: &[(String, String)]) -> String {
-    let mut sum = Sha256::new_with_prefix(hide_user_info(address).as_bytes());
+    let mut sum = Sha256::new();
+    sum.update(hide_user_info(address).as_bytes());
     for (name, value) in headers {
-        sum.update(format!("\n{name}: {value}"));
+        sum.update(format!("\n{name}: {value}").as_bytes());
     }
     hex(&sum.finalize())
 }

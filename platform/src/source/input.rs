@@ -10,7 +10,6 @@ use ccm_core::error::Cause;
 use ccm_core::host::{self, Processes};
 use ccm_core::text::hex;
 use nix::poll::{PollFd, PollFlags};
-use sha2::{Digest, Sha256};
 
 use crate::Linux;
 #[cfg(feature = "tls")]
@@ -18,6 +17,7 @@ use crate::net::download::Download;
 use crate::open::{open_named, open_regular};
 use crate::os::errno::{io_fault, is_missing, refusal};
 use crate::os::signals::{Progress, Woken};
+use crate::sha256::Sha256;
 
 use super::Answer;
 use super::address::Address;

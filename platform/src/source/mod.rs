@@ -67,8 +67,8 @@ pub struct Loaded {
 pub struct LoadOptions<'a> {
     /// The value of `--manifest`: a path inside a tarball.
     pub chosen: Option<&'a str>,
-    /// Whether a bundle gets [`Seal::digest`] as its [`Loaded::digest`], which saves hashing its
-    /// files a second time. Such a digest is not the revision that a server knows.
+    /// Whether the archive as a whole is not hashed. A tarball then has no [`Loaded::digest`], and a
+    /// bundle gets [`Seal::digest`], which is not the revision that a server knows.
     pub skips_revision: bool,
 }
 
@@ -172,10 +172,11 @@ fn load_rest(
         Unpacked::expecting(file_size.or(input.size()).unwrap_or(0))?
     };
     let mut whole = Summed::new(Cursor::new(head).chain(&mut *input));
-    if format == Format::Bundle && options.skips_revision {
+    // The target of `--host` tells a tarball from a folder by its digest.
+    if options.skips_revision && (format == Format::Bundle || received::site().is_none()) {
         whole.skip_digest();
     }
-    let mut reader = Reader::new(&mut whole);
+    let mut reader = Reader::buffered(&mut whole);
     let mut seal = None;
     let unpacked = match format {
         Format::Bundle => {

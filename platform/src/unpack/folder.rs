@@ -17,7 +17,7 @@ use nix::fcntl::OFlag;
 use nix::unistd::geteuid;
 use rustix::fs::{FlockOperation, flock};
 
-use crate::files::{empty_directory, remove_directory};
+use crate::files::{empty_directory, remove_private};
 use crate::open::is_trusted;
 use crate::os::errno::{io_fault, refusal};
 use crate::os::wide::open;
@@ -147,7 +147,7 @@ pub(crate) fn discard(path: &Path) -> std::io::Result<()> {
 
 /// Removes a folder; what cannot be removed stays for a later run.
 fn remove(path: &Path) {
-    let _ = remove_directory(&path.to_string_lossy(), true, false);
+    let _ = remove_private(&path.to_string_lossy());
 }
 
 /// Locks a folder for this process, without waiting.

@@ -146,7 +146,7 @@ impl<'a> Budget<'a> {
 
 /// Copies the content of a member, which must have the size that the archive says.
 pub(super) fn copy(from: &mut dyn Read, size: u64, to: &mut File, name: &str) -> Result<()> {
-    let mut buffer = [0; 16 * 1024];
+    let mut buffer = vec![0; size.clamp(1, 32 << 10) as usize];
     let mut copied = 0;
     loop {
         match from.read(&mut buffer) {
@@ -179,7 +179,11 @@ pub(super) fn copy(from: &mut dyn Read, size: u64, to: &mut File, name: &str) ->
 
 /// Reads exactly this many bytes, and drops them.
 pub(super) fn skip(from: &mut dyn Read, count: u64) -> std::io::Result<()> {
-    if std::io::copy(&mut from.take(count), &mut std::io::sink())? < count {
+    // Most counts are the padding of a tar block, for which `io::copy` would clear a large buffer.
+    let (mut block, padding) = ([0; 512], count % 512);
+    from.read_exact(&mut block[..padding as usize])?;
+    let rest = count - padding;
+    if rest > 0 && std::io::copy(&mut from.take(rest), &mut std::io::sink())? < rest {
         return Err(ErrorKind::UnexpectedEof.into());
     }
     Ok(())

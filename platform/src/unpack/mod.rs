@@ -8,9 +8,10 @@
 //! `room` and `space` decide where its files go, `links` creates its symlinks, and `apple` drops the
 //! metadata of macOS.
 
-use std::fs::{self, File, OpenOptions, Permissions};
+use std::collections::BTreeSet;
+use std::fs::{self, File, Permissions};
 use std::io::{Read, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use ccm_core::error::{Cause, Kind};
@@ -20,8 +21,11 @@ use ccm_core::text::modes::{STICKY, USUAL_MODE_FILE, UsualMode, is_document};
 use ccm_core::text::path;
 use ccm_core::value::{NameMap, NameSet};
 use ccm_core::{Error, Result};
+use nix::fcntl::{AT_FDCWD, OFlag};
+use nix::sys::stat::Mode;
 
 use crate::os::errno::io_fault;
+use crate::os::wide::openat;
 use crate::{Linux, root};
 
 mod apple;
@@ -58,7 +62,8 @@ use space::Space;
 #[derive(Debug)]
 pub struct Unpacked {
     space: Space,
-    directories: u32,
+    /// The names of the folders that were created.
+    directories: BTreeSet<String>,
     /// The name of the shallowest `manifest.yaml`.
     nearest: Option<String>,
     /// The path of that member.
@@ -97,7 +102,7 @@ impl Unpacked {
     fn new(space: Space) -> Self {
         Self {
             space,
-            directories: 0,
+            directories: BTreeSet::new(),
             nearest: None,
             manifest: None,
             modes: NameMap::default(),
@@ -145,16 +150,18 @@ impl Unpacked {
 
     /// Creates a directory, and its parents where they are missing.
     pub(crate) fn directory(&mut self, name: &str) -> Result<()> {
-        let path = self.folder().join(name);
-        if path.is_dir() {
+        if name.is_empty() || self.directories.contains(name) {
             return Ok(());
         }
         self.directories_above(name)?;
-        self.directories += 1;
+        let path = self.folder().join(name);
         // Ignore the umask, since `recurse` copies the mode.
         fs::create_dir(&path)
             .and_then(|()| fs::set_permissions(&path, Permissions::from_mode(0o755)))
-            .map_err(|error| io_fault("mkdir", name, &error))
+            .or_else(|error| if path.is_dir() { Ok(()) } else { Err(error) })
+            .map_err(|error| io_fault("mkdir", name, &error))?;
+        self.directories.insert(name.into());
+        Ok(())
     }
 
     fn directories_above(&mut self, name: &str) -> Result<()> {
@@ -172,13 +179,15 @@ impl Unpacked {
         self.directories_above(name)?;
         let path = self.folder().join(name);
         let fail = |error: std::io::Error| io_fault("write", name, &error);
-        let mut file = OpenOptions::new()
-            .write(true)
-            .create(true)
-            .truncate(true)
-            .mode(0o600)
-            .open(&path)
-            .map_err(fail)?;
+        // Unlike the standard library's, this call takes no second one with musl.
+        let flags = OFlag::O_WRONLY | OFlag::O_CREAT | OFlag::O_TRUNC | OFlag::O_CLOEXEC;
+        let created = openat(
+            AT_FDCWD,
+            path.as_path(),
+            flags,
+            Mode::S_IRUSR | Mode::S_IWUSR,
+        );
+        let mut file = File::from(created.map_err(|errno| fail(errno.into()))?);
         fill(&mut file)?;
         self.note_mode(name, mode & !STICKY);
         if let Some(ids) = self.setuid.get_mut(name) {
@@ -358,7 +367,7 @@ impl Tree for Unpacked {
     }
 
     fn directories(&self) -> u32 {
-        self.directories
+        u32::try_from(self.directories.len()).unwrap_or(u32::MAX)
     }
 
     fn reserve(&mut self, size: u64, holes: u64) -> Result<()> {

@@ -12,6 +12,7 @@ use tar::{EntryType, Header};
 use super::extended::Extended;
 use super::member::{Budget, Limits, Link, Tree, copy, keep_time, skip, stoppable, unreadable};
 use crate::Linux;
+use crate::reader::Reader;
 
 /// The tar block size. One block is also enough to detect every supported format.
 pub(crate) const BLOCK: usize = 512;
@@ -29,9 +30,10 @@ fn is_end(header: &Header) -> bool {
 
 /// Whether the checksum of a header is right.
 fn is_sound(header: &Header) -> bool {
-    let mut summed = header.clone();
-    summed.set_cksum();
-    header.cksum().ok() == summed.cksum().ok()
+    // The field of the checksum counts as spaces.
+    let sum = |bytes: &[u8]| bytes.iter().map(|byte| u32::from(*byte)).sum::<u32>();
+    let field = &header.as_old().cksum;
+    header.cksum().ok() == Some(sum(header.as_bytes()) - sum(field) + sum(&[b' '; 8]))
 }
 
 /// Adds each member of a tar stream to a tree. `name` is used in errors.
@@ -52,7 +54,7 @@ pub(super) fn read(
         budget: Budget::new(limits),
     };
     members
-        .all(&mut stoppable(tar, machine), limits)
+        .all(&mut Reader::buffered(stoppable(tar, machine)), limits)
         .map_err(|error| error.doing(format!("unpacking {name}")))
 }
 

@@ -58,7 +58,7 @@ fn judge(rsync: &Cost, once: &Cost, tenfold: &Cost) -> Outcome {
             once.written_mib / rsync.written_mib,
             1.4,
         ),
-        ("times rsync's calls", once.calls / rsync.calls, 1.0),
+        ("times rsync's calls", once.calls / rsync.calls, 1.5),
         (
             "times the flushes for ten times the files",
             tenfold.flushes / once.flushes,

@@ -15,6 +15,7 @@ mod instructions;
 pub mod linear;
 mod memory;
 mod network;
+mod overlay;
 mod packages;
 mod publish;
 mod roles;
@@ -76,6 +77,10 @@ pub struct Flags {
     #[argh(switch)]
     copy: bool,
     #[argh(switch)]
+    overlay: bool,
+    #[argh(option)]
+    folder: Option<PathBuf>,
+    #[argh(switch)]
     first_run: bool,
     #[argh(switch)]
     capture: bool,
@@ -88,8 +93,12 @@ pub struct Flags {
 pub fn run(flags: Flags) -> Outcome {
     ensure!(flags.network || !flags.faults, "--faults needs --network");
     ensure!(
-        flags.transfers || flags.old.is_none(),
-        "--old needs --transfers"
+        flags.transfers || flags.overlay || flags.old.is_none(),
+        "--old needs --transfers or --overlay"
+    );
+    ensure!(
+        flags.overlay || flags.folder.is_none(),
+        "--folder needs --overlay"
     );
     let ccm = || flags.ccm.clone().map_or_else(release, Ok);
     let kinds = [
@@ -101,13 +110,14 @@ pub fn run(flags: Flags) -> Outcome {
         flags.publish,
         flags.tarball,
         flags.copy,
+        flags.overlay,
         flags.first_run,
         flags.capture,
         flags.transfers,
     ];
     ensure!(
         kinds.iter().filter(|is_chosen| **is_chosen).count() <= 1,
-        "--count, --linear, --network, --site, --ssh, --publish, --tarball, --copy, --first-run, --capture and --transfers cannot be used together"
+        "--count, --linear, --network, --site, --ssh, --publish, --tarball, --copy, --overlay, --first-run, --capture and --transfers cannot be used together"
     );
     match flags {
         Flags { count: true, .. } => count(),
@@ -121,6 +131,7 @@ pub fn run(flags: Flags) -> Outcome {
         Flags {
             first_run: true, ..
         } => first_run::run(&ccm()?),
+        Flags { overlay: true, .. } => overlay::run(&ccm()?, flags.old, flags.folder),
         Flags { capture: true, .. } => capture::run(&ccm()?),
         Flags {
             transfers: true, ..
@@ -165,7 +176,7 @@ fn beside_floor(ccm: PathBuf) -> Outcome {
     let (many, _) = files(&ccm, &floor, &folder, 10_000)?;
     let of = |a: Figure, b: Figure| a.cpu.as_secs_f64() / b.cpu.as_secs_f64();
     println!(
-        "  1,000 converged: {:.2} times the floor's CPU (the goal is 2)",
+        "  1,000 converged: {:.2} times the floor's CPU",
         of(thousand, floor_thousand)
     );
     println!(

@@ -165,6 +165,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("python3", ForCases("python3")),
     ("python3-venv", ForCases("python3-venv")),
     ("rpmbuild", ForCases("rpm")),
+    ("rsync", ForCases("rsync")),
     ("runsv", ForCases("runit")),
     ("squid", ForCases("squid")),
     ("setcap", ForCases("libcap2-bin")),

@@ -138,9 +138,13 @@ impl Pending {
         let Some((_, owed)) = self.retired.owed.iter().find(is_due) else {
             return;
         };
-        let is_in_use = |other: &Text| {
-            let mut all = self.subscribers.iter();
-            all.any(|subscriber| self.key(&subscriber.resource).as_ref() == Some(other))
+        let is_in_use = |other: &str| {
+            let route = &other[..other.rfind('\n').map_or(0, |end| end + 1)];
+            self.children.contains_key(route)
+                || self
+                    .unread
+                    .iter()
+                    .any(|unread| route.starts_with(&**unread))
         };
         // The old key may as well be that of another application, which is not due.
         let mut alike = known.iter().filter(|other| is_alike(other));

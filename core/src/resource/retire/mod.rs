@@ -383,6 +383,8 @@ pub(crate) fn is_read_for_access(path: &str, finder: &Finder<'_>) -> bool {
         || user::is_for_ssh(path, finder)
 }
 
+/// The kind of a symlink, also of one that a copy makes.
+pub(crate) const LINK: &str = link::Link::NAME;
 /// The reason for a file or link that is not own.
 const REPLACED: &str = "the site has not created it, and ccm cannot bring back what was there. To \
                         retire it, `adopt` it in a revision that still names it";

@@ -162,16 +162,16 @@ impl Difference {
         path: &dyn Fn(&P) -> String,
         mut show: impl FnMut(&P) -> Self,
     ) -> Self {
-        let mut all = Vec::from_iter(removed.iter().map(|path| Self::of_path("remove", path)));
-        let mut bytes = 0;
-        for file in written {
-            let shown = match bytes {
-                ..MOST_BYTES => show(file),
-                _ => Self::of_path("write", &path(file)),
-            };
+        let mut all = Vec::from([Self::of_paths("remove", &mut removed.iter().cloned())]);
+        let (mut written, mut bytes) = (written.iter(), 0);
+        while bytes < MOST_BYTES
+            && let Some(file) = written.next()
+        {
+            let shown = show(file);
             bytes += shown.0.iter().map(Part::len).sum::<usize>();
             all.push(shown);
         }
+        all.push(Self::of_paths("write", &mut written.map(path)));
         Self::joined(all)
     }
 
@@ -214,20 +214,27 @@ impl Difference {
     /// A one-line description of an action that does not change file content.
     #[must_use]
     pub(crate) fn of_path(verb: &str, path: &str) -> Self {
-        let head = format!("{verb} {}\n", in_one_line(path));
-        Self(
-            [Part {
-                head,
-                content: None,
-                is_private: false,
-            }]
-            .into(),
-        )
+        Self::of_paths(verb, &mut core::iter::once(path.into()))
+    }
+
+    /// As [`Difference::of_path`] for each path, in one part, since there may be thousands.
+    fn of_paths(verb: &str, paths: &mut dyn Iterator<Item = String>) -> Self {
+        let head: String = paths
+            .map(|path| format!("{verb} {}\n", in_one_line(&path)))
+            .collect();
+        let part = (!head.is_empty()).then_some(Part {
+            head,
+            content: None,
+            is_private: false,
+        });
+        Self(part.into_iter().collect())
     }
 
     /// Several changes, one after the other.
     pub(crate) fn joined(all: Vec<Self>) -> Self {
-        Self(all.into_iter().flat_map(|it| it.0).collect())
+        let mut parts = Vec::with_capacity(all.iter().map(|it| it.0.len()).sum());
+        parts.extend(all.into_iter().flat_map(|it| it.0));
+        Self(parts)
     }
 
     /// Formats the diff. `placeholder` gets each file's path and whether it is private, and may

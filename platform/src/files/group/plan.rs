@@ -13,13 +13,29 @@ use crate::files::overlay::{self, OVERLAY};
 use crate::files::target::Target;
 use crate::files::{order, remove};
 use crate::open::split;
-use crate::os::wide::{FileSystem, descriptor_limit, fstatfs};
+use crate::os::wide::{FileSystem, descriptor_limit, fstatfs, stat};
 use crate::writable::remount;
 
 /// Whether there are enough changes for groups, and enough descriptors.
 pub(super) fn may_group(machine: &Linux, changes: &[PathChange]) -> bool {
     (changes.len() >= MANY || has_costly_links(machine, changes))
         && descriptor_limit().is_ok_and(|limit| limit >= DESCRIPTORS)
+        && !would_flush_the_site(machine, changes)
+}
+
+/// Whether the changes come from a site that is unpacked on their own disk, where a group would write
+/// all of it. Single changes need few flushes too, if that disk keeps their order.
+fn would_flush_the_site(machine: &Linux, changes: &[PathChange]) -> bool {
+    let is_on_its_disk = |source: String| {
+        let first = open(machine, &changes[0].path)?;
+        let device = order::deferring_device(first.directory.as_fd())?;
+        Some(stat(&source).ok()?.st_dev == device)
+    };
+    let source = changes.iter().find_map(PathChange::source);
+    changes.len() <= MOST_SINGLE
+        && (source.filter(|source| machine.confined.is_private(source)))
+            .and_then(is_on_its_disk)
+            .unwrap_or(false)
 }
 
 /// Whether there are several new symlinks on an overlay with an unknown upper layer. Made singly,
@@ -111,6 +127,8 @@ fn fitting<'a>(changes: &'a [PathChange], system: &FileSystem) -> &'a [PathChang
 
 /// A group of fewer changes would save no flushes.
 const SMALLEST: usize = 5;
+/// Above this number, single changes cost more than writing the unpacked site.
+const MOST_SINGLE: usize = 1000;
 /// The maximum number of changes in a group.
 const LARGEST: u64 = 1024;
 /// The lowest limit of open files with which a staging directory is used.

@@ -18,9 +18,9 @@ use std::os::unix::fs::FileExt;
 use ccm_core::span::Source;
 use ccm_core::value::json::{self, JsonStyle};
 use ccm_core::value::{Paged, Text, Value};
-use sha2::{Digest, Sha256};
 
 use crate::read_up_to;
+use crate::sha256::Sha256;
 
 /// The first line, with the version of the format.
 pub(super) const MAGIC: &[u8] = b"ccm journal 1\n";
@@ -107,7 +107,7 @@ fn copy(
         to.write_all(&chunk)?;
         left -= chunk.len() as u64;
     }
-    Ok(hasher.finalize().into())
+    Ok(hasher.finalize())
 }
 
 /// The location of a record's content in the journal.

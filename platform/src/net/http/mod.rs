@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 
 use ccm_core::error::Cause;
 use ccm_core::{Error, Result};
-use sha2::{Digest, Sha256};
 use ureq::config::RedirectAuthHeaders;
 use ureq::http::{Response, StatusCode};
 use ureq::unversioned::resolver::DefaultResolver;
@@ -19,6 +18,7 @@ use super::download::{Download, Pipe};
 use super::tls;
 use crate::os::errno::refusal;
 use crate::reader::Reader;
+use crate::sha256::Sha256;
 use crate::source::Answer;
 use crate::unpack::Compression;
 

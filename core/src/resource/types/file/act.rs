@@ -9,12 +9,13 @@ use super::shared::SharedFile;
 use super::{Action, Change, Ensure, File, Source, caused_by, copied, owners, settings, tree};
 use crate::error::{Cause, Error, LackKind, Result};
 use crate::host::{
-    Attributes, Check, Content, ExpectedContent, ExpectedWrite, FileKind, Host, Written,
+    Attributes, Check, Content, ExpectedContent, ExpectedWrite, FileKind, Host, Stat, Written,
 };
 use crate::resource::property::RawText;
 use crate::resource::system::default_validate::Target;
 use crate::resource::system::diff::{Difference, FileChange, Side, has_private_mode};
 use crate::resource::system::document::Revision;
+use crate::resource::system::owner::SETGID;
 use crate::resource::system::owner::{self, Inherited};
 use crate::resource::system::paths::missing_parents;
 use crate::resource::system::paths::{make_parents, written_in_place};
@@ -126,6 +127,7 @@ pub(super) fn carry_out(
     if wanted.manages_entries() {
         let changes = match action {
             Action::Copy(changes) => changes,
+            Action::MakeDirectory(changes) if passes_nothing_on(wanted, path, host)? => changes,
             // New paths inherit from the directory, which has just changed.
             _ => {
                 let (top, is_new) = (path, false);
@@ -135,6 +137,15 @@ pub(super) fn carry_out(
         tree::write(wanted, changes, cache, host)?;
     }
     Ok(done)
+}
+
+/// Whether a new directory gives its paths no owner or group, as was assumed while it was missing.
+fn passes_nothing_on(wanted: &File, path: &str, host: &dyn Host) -> Result<bool> {
+    let is_plain = |new: Stat| (new.uid, new.gid) == host.current() && new.mode & SETGID == 0;
+    Ok(wanted.owner.is_none()
+        && wanted.group.is_none()
+        && wanted.mode.is_none()
+        && host.stat(path)?.is_some_and(is_plain))
 }
 
 /// Refuses to close `/` or to give it away. That is never meant: an expression in the path was

@@ -14,13 +14,14 @@ use crate::text::address::is_remote;
 use crate::text::path;
 use crate::yaml::Node;
 
-/// Reports a source with a merge conflict, or with code, which `source` copies unevaluated.
+/// Reports a source with a merge conflict, or with code, which `source` copies unevaluated. In a
+/// directory, also reports placeholder files.
 pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) {
     let (Some(Source(source)), Some(files)) = (&wanted.source, env.files()) else {
         return;
     };
     let is_copied = wanted.ensure == Ensure::Present || wanted.is_tree();
-    if !is_copied || !wanted.template || is_remote(source) || env.world().is_for_paths() {
+    if !is_copied || is_remote(source) || env.world().is_for_paths() {
         return;
     }
     let old_size = |target: &str| {
@@ -28,7 +29,8 @@ pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) {
         Some(old?.ok()??.size)
     };
     let examine = |path: &str, found: &Stat| {
-        if found.kind == FileKind::Regular
+        if wanted.template
+            && found.kind == FileKind::Regular
             && (1..=SEARCHED).contains(&found.size)
             && let Ok(bytes) = files.read(path, SEARCHED)
             && let Some(text) = text_of(&bytes)
@@ -46,14 +48,22 @@ pub(super) fn examine_source(wanted: &File, common: &Common, env: &Env<'_>) {
         }
     };
     if wanted.is_tree() {
-        // Errors are reported when the source is copied.
-        let _ = tree::list(wanted, files, &mut |below, found| {
-            // A conflict changes the size, so a converged folder is not read twice.
-            if old_size(&path::join(&[&common.name, below])) != Some(found.size) {
-                examine(&path::join(&[source, below]), found);
+        let is_checked = env.checks_source(source);
+        let visit = &mut |below: &str, found: &Stat| {
+            let target = path::join(&[&common.name, below]);
+            // A conflict or a placeholder changes the size, so a converged folder is not read twice.
+            if found.kind == FileKind::Regular && old_size(&target) != Some(found.size) {
+                let file = path::join(&[source, below]);
+                if is_checked {
+                    wanted.note_stand_in(&file, Some(found.size), &target, env);
+                }
+                examine(&file, found);
             }
-        });
-    } else if (wanted.replace || old_size(&common.name).is_none())
+        };
+        // Errors are reported when the source is copied.
+        let _ = (is_checked || wanted.template).then(|| tree::list(wanted, files, visit));
+    } else if wanted.template
+        && (wanted.replace || old_size(&common.name).is_none())
         && let Ok(Some(found)) = files.stat_target(source)
     {
         examine(source, &found);

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use super::block::{self, After};
 use super::look::source_size;
-use super::{Ensure, File, Part, tree};
+use super::{Ensure, File, Part};
 use crate::error::{Allowed, Error, Result};
-use crate::host::{Content, Download, FileKind, Files, Host};
+use crate::host::{Content, Download, Files, Host};
 use crate::render::Env;
 use crate::resource::Common;
 use crate::resource::property::read::Input;
@@ -18,7 +18,6 @@ use crate::resource::system::paths::locate_source;
 use crate::resource::system::real_path;
 use crate::resource::system::sources::Copied;
 use crate::text::address::is_remote;
-use crate::text::path;
 use crate::text::stand_in::StandIn;
 use crate::value::{Text, Value};
 
@@ -128,7 +127,8 @@ impl File {
         Some(block::changed(self, &common, Some(&old)).ok()? == After::Same)
     }
 
-    /// Checks the source of a file or directory that is copied; see [`Copied::check`].
+    /// Checks the source of a file or directory that is copied; see [`Copied::check`]. The files in a
+    /// directory are left to `slips`.
     pub(super) fn check_copied(&self, common: &Common, env: &Env<'_>) -> Result<()> {
         let is_copied = self.ensure == Ensure::Present || self.is_tree();
         let (Some(Source(source)), Some(files)) = (&self.source, env.files()) else {
@@ -157,13 +157,6 @@ impl File {
             let is_locked = self.note_stand_in(source, size, target, env);
             return if is_locked { Ok(()) } else { checked };
         }
-        // Errors are reported when the source is copied.
-        let _ = tree::list(self, files, &mut |below, found| {
-            if found.kind == FileKind::Regular {
-                let [source, target] = [&**source, target].map(|top| path::join(&[top, below]));
-                self.note_stand_in(&source, Some(found.size), &target, env);
-            }
-        });
         Ok(())
     }
 
@@ -177,7 +170,13 @@ impl File {
 
     /// Notes a slip if `source` is a placeholder file, unless it may not be written to `target`.
     /// Returns whether writing it would be a mistake.
-    fn note_stand_in(&self, source: &str, size: Option<u64>, target: &str, env: &Env<'_>) -> bool {
+    pub(super) fn note_stand_in(
+        &self,
+        source: &str,
+        size: Option<u64>,
+        target: &str,
+        env: &Env<'_>,
+    ) -> bool {
         let Some(files) = env.files() else {
             return false;
         };

@@ -9,12 +9,11 @@ use alloc::string::String;
 
 use super::{list, list_source};
 use crate::host::{FileKind, Host, IsIgnored};
-use crate::resource::retire::{CONTENT, Collector, Declaration, Ownership};
+use crate::resource::retire::{CONTENT, Collector, Declaration, LINK, Ownership};
 use crate::resource::system::managed::with_parents;
 use crate::resource::system::submodule;
 use crate::resource::things::Detail;
 use crate::resource::types::file::{File, Source};
-use crate::resource::types::link::Link;
 use crate::resource::{Ready, Resource};
 use crate::text::path;
 use crate::value::NameSet;
@@ -61,7 +60,7 @@ pub(in super::super) fn declare(copy: &File, to: &mut Collector<'_>) {
     let _ = list(copy, host, &mut |below, found| {
         let (kind, part): (_, &[&str]) = match found.kind {
             FileKind::Regular => (File::NAME, &[CONTENT]),
-            FileKind::Symlink => (Link::NAME, &[]),
+            FileKind::Symlink => (LINK, &[]),
             FileKind::Directory | FileKind::Special(_) => return,
         };
         let path = [top, "/", below].concat();
