@@ -65,10 +65,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pieces_give_the_digest_of_the_core() {
+    fn pieces_give_the_digest_of_the_whole() {
         let (bytes, mut sum) = ([7; 1000], Sha256::new());
         bytes.chunks(37).for_each(|piece| sum.update(piece));
-        let digest = ccm_core::text::hex(&sum.finalize());
-        assert_eq!(digest, ccm_core::text::sha256(&bytes));
+        let whole = <sha2::Sha256 as sha2::Digest>::digest(bytes);
+        assert_eq!(sum.finalize()[..], whole[..]);
     }
 }

@@ -32,6 +32,7 @@ impl Observer for Listed {
             words.extend(delta.details().to.iter().map(|to| format!("to {to}")));
             words.extend(
                 delta
+                    .details()
                     .because
                     .iter()
                     .map(|all| format!("because {}", all.join("+"))),

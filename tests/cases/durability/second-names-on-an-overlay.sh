@@ -20,7 +20,7 @@ overlay() {
 # links NAMES SYNCS: the run must give these files a second name, and call syncfs so often.
 links() {
     ends 0 strace -f -o calls -e trace=linkat,syncfs ccm apply m.yaml
-    has_text <(echo "linked:" $(grep ' linkat(' calls | cut -d'"' -f2)) "linked:$1"
+    has_text <(grep ' linkat(' calls | cut -d'"' -f2 | xargs echo linked:) "linked:$1"
     has_text <(grep -c 'syncfs(' calls) "$2"
     [ -z "$(find /srv -name '*.ccm')" ] || fail "a hidden name stays"
 }

@@ -1,4 +1,4 @@
-# /var/log belongs to the group of the log daemon, as on Ubuntu. An overlay from git adds a folder below it.
+# The folder /var/log belongs to the group of the log daemon, as on Ubuntu. An overlay from git adds a folder below it.
 # Right: /var/log keeps its mode, so the daemon can still create files.
 . "$LIB/overlay-checkout.sh"
 useradd -r logger; chgrp logger /var/log; chmod 775 /var/log

@@ -9,7 +9,7 @@
 //! end      writes the record, if it has changed                                     save
 //! ```
 //!
-//! A run in which every entry is declared skips both phases. Each member of [`Retiring`] has its own
+//! A run in which every entry is declared skips both phases. Each member of `Retiring` has its own
 //! file. Besides, `survey` evaluates resources outside of their turn, and `needs` keeps what a
 //! staying thing needs. What differs between the types is in `resource::retire`.
 
