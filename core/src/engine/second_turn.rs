@@ -7,7 +7,8 @@
 //!
 //! A refresh may stop or start a service, or overwrite a file, that a later resource has settled. If
 //! it does, that resource runs again too, as it was evaluated in its first turn. After a subscriber
-//! that has only followed a second turn, the guards of the later commands are asked again too.
+//! that has only followed a second turn, so does each later command whose guard the second
+//! turns have opened.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -70,17 +71,46 @@ pub(super) fn note(index: usize, event: &Event, stage: &mut Stage<'_>) {
         && !event.may_run_once
     {
         turns.push(Turn::Files(index, resource.clone()));
-    } else if stage.session.has_subscriber && !follows && is_guarded(resource, outcome.changed) {
+    } else if stage.session.has_subscriber && !follows && is_guarded(resource) {
         turns.push(Turn::Command(index, resource.clone()));
     }
 }
 
-/// Whether a command stays idle from now on, unless the machine changes.
-fn is_guarded(resource: &Ready, has_run: bool) -> bool {
-    let gives = |name| resource.common.gives(name);
+fn is_guarded(resource: &Ready) -> bool {
+    let mut guards = ["unless", "onlyif", "creates"].into_iter();
     resource.kind.interaction.is_command
         && !resource.reboots()
-        && (gives("unless") || gives("creates") || (gives("onlyif") && !has_run))
+        && guards.any(|name| resource.common.gives(name))
+}
+
+/// Keeps only the commands whose guards are closed before the second turns, and that come after a
+/// subscriber which `may_chain`: one that is not `due`, and follows something other than a path.
+fn keep_idle_commands(
+    turns: &mut Vec<Turn>,
+    (due, plan): (&BTreeSet<usize>, &Plan),
+    may_chain: &mut bool,
+    stage: &mut Stage<'_>,
+) {
+    turns.retain_mut(|turn| {
+        match turn {
+            Turn::Subscriber(index, first) => {
+                let is_due = |own: &Planned| due.contains(&address(own));
+                let mut followed = first.common.subscribe.iter();
+                *may_chain |= !plan.resources.get(*index).is_some_and(is_due)
+                    && followed.any(|to| !to.name().starts_with('/'));
+            }
+            Turn::Command(_, command) => {
+                return *may_chain
+                    && unwritten::is_in_place(command, &RunCache::default(), stage.host);
+            }
+            Turn::Role(role) => {
+                let Role { turns, plan, .. } = &mut **role;
+                keep_idle_commands(turns, (due, plan), may_chain, stage);
+            }
+            Turn::Service(..) | Turn::Files(..) => {}
+        }
+        true
+    });
 }
 
 /// Notes for each service whether it runs. Drops the resources whose files have changed already,
@@ -120,6 +150,7 @@ pub(super) fn give(plan: &Plan, run: &Run, tally: &mut Tally, stage: &mut Stage<
     if !due.is_empty() || stage.session.pending.has_late_retirement() {
         let mut were_running = NameMap::default();
         observe(&mut turns, &mut were_running, &RunCache::default(), stage);
+        keep_idle_commands(&mut turns, (&due, plan), &mut false, stage);
         stage.session.recorder.is_second_turn = true;
         let mut pass = Pass {
             due,

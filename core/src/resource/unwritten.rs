@@ -45,7 +45,7 @@ pub(crate) fn is_in_event(event: Stored<'_>, files: &dyn Files) -> bool {
         )
 }
 
-/// Whether a resource that was skipped would have had nothing to do.
+/// Whether a resource would have nothing to do. That runs the guards of a command.
 pub(crate) fn is_in_place(resource: &Ready, cache: &RunCache, host: &mut dyn Host) -> bool {
     let ask = Ask {
         tell: &mut |_| {},
@@ -56,6 +56,7 @@ pub(crate) fn is_in_place(resource: &Ready, cache: &RunCache, host: &mut dyn Hos
     };
     let options = StepOptions {
         noop: true,
+        noop_guards: resource.kind.interaction.is_command,
         ..StepOptions::default()
     };
     (resource.take(options, ask, host)).is_ok_and(|result| result.would.is_none())

@@ -1,4 +1,4 @@
-# Root's only key gets `from=`, `command=` or other spaces, or is replaced by an ECDSA key. This Dropbear lacks that type, as OpenWrt's does: the case renames it in
+# Root's only key gets `from=` or other spaces, or is replaced by one with `command=` or ECDSA. This Dropbear lacks that type, as OpenWrt's does: the case renames it in
 # the program. The site has no `retire`.
 # Right: the resource fails, and root still logs in. It succeeds if the run also brings sshd.
 . "$LIB/dropbear.sh"
@@ -9,7 +9,7 @@ manifest <<<"- user: [root: {authorized_keys: ['from=\"127.0.0.1\" $old']}]"; re
 manifest <<<"- user: [root: {only_keys: true, authorized_keys: ['$(cat new.pub)']}]"; refuses 4 Dropbear; lets_in root old
 manifest <<<"- user: [root: {authorized_keys: ['$old', '$(cat new.pub)']}]"; applies; reports Dropbear ecdsa
 lets_in root old; keeps_out root new
-for key in "${old/ /  }" "${old% *}"$'\tname' "command=\"true\" $old"; do
+for key in "${old/ /  }" "${old% *}"$'\tname' "command=\"true\" $(public_key backup)"; do
     manifest <<<"- user: [root: {only_keys: true, authorized_keys: ['$key']}]"; refuses 4 'last way in'; lets_in root old
 done
 manifest <<END; applies

@@ -28,7 +28,7 @@ use crate::resource::system::managed::with_parents;
 use crate::resource::system::{real_path, text_file};
 use crate::resource::{Common, Context, Extent, Ready, RunCache};
 use crate::text::passwd::NAME;
-use crate::text::path;
+use crate::text::{bytes, path};
 use crate::value::{NameMap, NameSet};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -37,7 +37,7 @@ enum Threat {
     NoKey,
     /// Dropbear ignores each key that the account will have.
     IgnoredKeys,
-    /// Each key that the account will have has `command=`.
+    /// `only_keys` replaces all keys by others, which have `command=`.
     ForcedCommands,
     /// The keys stay in the old home.
     NewHome,
@@ -64,7 +64,7 @@ impl User {
                 (paths.unwrap_or_default().iter()).any(|path| opens_shell(path, host))
             };
             tables.entry(File::Passwd, name).is_some()
-                && ((self.drops_keys(common) && has_key())
+                && (((self.drops_keys(common) || self.has_only_commands()) && has_key())
                     || self.missing_shell(name, &tables, host).is_some()
                     || self.locks_keys(name, &tables, host)
                     || self.changes_keys_of_dropbear(name, &tables, cache, host))
@@ -118,6 +118,12 @@ impl User {
             }
         }
         Ok(())
+    }
+
+    /// Whether `only_keys` leaves keys, and each of them has `command=`.
+    fn has_only_commands(&self) -> bool {
+        let mut keys = self.key_lines().filter_map(Key::parse).peekable();
+        self.only_keys && keys.peek().is_some() && keys.all(|key| key.has_command())
     }
 
     /// The account's new shell, if a login cannot start it.
@@ -206,11 +212,10 @@ impl Guard<'_> {
                     .then(|| Error::invalid(text).about("authorized_keys"))
             }
             Threat::ForcedCommands => {
-                let mut keys = user.key_lines().filter_map(Key::parse);
-                let is_forced = !seen.key_files.is_empty() && keys.any(|key| key.has_command());
-                let text = format!("each key of {name} would have command=, and give no shell");
-                (is_forced && self.loses_keys(|account| account.has_key))
-                    .then(|| Error::invalid(text).about("authorized_keys"))
+                let text = format!("only new keys with command= would be left to {name}");
+                let error = || Error::invalid(text).with_hint("keep one of the present keys");
+                (self.gives_only_new_commands() && self.loses_keys(|account| account.has_key))
+                    .then(|| error().about("authorized_keys"))
             }
             Threat::NewHome => {
                 let text = user.new_home_warning(cx, seen, host)?;
@@ -270,6 +275,22 @@ impl Guard<'_> {
         };
         any_on(Side::Earlier, cx, host, &is_given)
             || (may_follow && any_on(Side::Later, cx, host, &|other| self.opens(threat, other)))
+    }
+
+    /// Whether the resource drops other keys for new ones with `command=`. A present key that gets a
+    /// command is meant to have it, and that may start a shell.
+    fn gives_only_new_commands(&self) -> bool {
+        let is_present = |key: Key<'_>| {
+            let mut old = self
+                .seen
+                .key_files
+                .iter()
+                .map(|file| Foreseen::now(self).content(&file.path));
+            old.any(|content| bytes::contains(&content, key.encoded.as_bytes()))
+        };
+        !self.seen.key_files.is_empty()
+            && self.user.has_only_commands()
+            && !self.user.key_lines().filter_map(Key::parse).any(is_present)
     }
 
     /// Whether a resource is going to install OpenSSH's server.

@@ -133,7 +133,8 @@ properties! {
     ///   another resource might copy them, ccm checks this at the end of the run.
     /// - The new `shell` is not an installed program, or with Dropbear is not in `/etc/shells`.
     ///   ccm accepts it if a later resource writes it, or installs a package of that name.
-    /// - Each key that is left has `command=`, or Dropbear is the only server and ignores it.
+    /// - `only_keys` replaces all keys by new ones with `command=`.
+    /// - Dropbear is the only server, and would ignore all keys that are left.
     /// - The password gets locked, and sshd has no `UsePAM yes`.
     ///
     /// Usually ccm just warns, and for a locked password says nothing. The resource fails in
