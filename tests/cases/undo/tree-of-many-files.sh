@@ -1,6 +1,6 @@
 # A site copies an application of 20,000 small files, which is the most that a bundle may hold, and links to it.
 # Right: the dry run, the run with a journal, the list of runs and the undo each take at most 16 MiB.
-# So does a run that purges the copy and replaces all its files, and its undo.
+# So does a run that purges the copy and replaces all its files, and its undo. A diff names every path, and may add 6 MiB.
 # Tier: system
 . "$LIB/load.sh"
 release() {
@@ -16,7 +16,7 @@ manifest site/manifest.yaml <<'END'
 - link: [/srv/current: {target: /srv/app}]
 END
 small 'the dry run' ccm apply --noop site
-small 'the dry run with a diff' ccm apply --noop --diff site
+MOST=$((MOST + 6144)) small 'the dry run with a diff' ccm apply --noop --diff site
 small 'the run' ccm apply --undoable site; has old
 small history ccm history
 
