@@ -217,6 +217,7 @@ const NEEDS: &[(&str, Source)] = &[
     ("prometheus", ForSlowCases("prometheus")),
     ("promtool", ForSlowCases("prometheus")),
     ("qemu-arm-static", ForSlowCases("qemu-user-static")),
+    ("qemu-mips-static", ForSlowCases("qemu-user-static")),
     ("sfdisk", ForSlowCases("fdisk")),
     ("tcsh", ForSlowCases("tcsh")),
     ("unattended-upgrade", ForSlowCases("unattended-upgrades")),
