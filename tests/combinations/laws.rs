@@ -78,7 +78,8 @@ fn names_changes(machine: &mut impl Machine, site: &Site) -> Verdict {
 }
 
 /// A subscriber is refreshed once if anything that it names has changed, and otherwise not. It
-/// gets a second turn only for a later change, and always if it has seen that name before.
+/// gets a second turn only for a later change or for the second turn of an earlier resource, and
+/// always for a later change if it has seen that name before.
 pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
     // If one manifest has the same whole file twice, only the last one counts, as in the reference.
     let drop_repeated = |resources: &mut Vec<Resource>| {
@@ -108,7 +109,18 @@ pub(crate) fn refreshes(machine: &mut impl Machine, site: &Site) -> Verdict {
             let has_name = |before: usize| run.events[before]["name"] == run.events[*later]["name"];
             (0..at).any(|before| is_named(all[before]) && has_name(before))
         };
-        if again > usize::from(!late.is_empty()) || (again == 0 && late.iter().any(is_seen)) {
+        let has_changed_again = |before: usize| {
+            let is_same = |event: &serde_json::Value| {
+                ["type", "name"]
+                    .iter()
+                    .all(|key| event[key] == run.events[before][key])
+            };
+            let mut turns = all.len()..run.events.len();
+            turns.any(|turn| is_same(&run.events[turn]) && run.has(turn, "changed"))
+        };
+        let may_repeat = !late.is_empty()
+            || (0..at).any(|before| is_named(all[before]) && has_changed_again(before));
+        if again > usize::from(may_repeat) || (again == 0 && late.iter().any(is_seen)) {
             return Err(format!("{} has {again} second turns", subscriber.id()));
         }
         let is_right = if subscriber.has("refreshonly") {
