@@ -282,7 +282,8 @@ pub(crate) fn without_edits(site: &Site) -> Site {
         let is_edited = |to: &&str| {
             let path = to.split_once('#').map_or("", |(_, path)| path);
             let has_path = |own: &String| {
-                own == path || (resource.kind == "scaffold" && path.starts_with(own))
+                let is_tree = resource.kind == "scaffold" || resource.has("recurse");
+                own == path || (is_tree && path.starts_with(own))
             };
             !resource.is(to) && places(resource).iter().any(has_path)
         };

@@ -210,7 +210,11 @@ impl Pass<'_, '_> {
             {
                 self.repeat(index, &first, plan, run)
             }
-            Turn::Command(index, first) if self.has_chained && self.may_repeat() => {
+            Turn::Command(index, first)
+                if self.has_chained
+                    && self.may_repeat()
+                    && !unwritten::is_in_place(&first, &self.files, self.stage.host) =>
+            {
                 self.repeat(index, &first, plan, run)
             }
             Turn::Service(..) | Turn::Files(..) | Turn::Command(..) => ControlFlow::Continue(()),
