@@ -18,7 +18,6 @@ after 'sed -i s/shared_data/shared_dta/ hosts/nas/manifest.yaml' shared_dta
 after "add nas <<<'- apply: [own-role: {}]'" own-role
 after "add nas <<<'- file: [/srv/a: {ensure: present, source: own-file}]'" own-file
 after "echo 'data: {token: a}' >common.age" 'is not encrypted'
-after 'sed -i "s,../../common.age,/case/good/common.age," hosts/nas/manifest.yaml' 'relative path'
 after 'sed -i "s,../../data/all,/case/good/data/all," hosts/nas/manifest.yaml' 'relative path'
 
 mkdir site; echo 'data: {token: lantern}' >site/clear.yaml; echo A=1 >site/.env; echo .env >.gitignore

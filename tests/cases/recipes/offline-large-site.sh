@@ -6,6 +6,8 @@ used_machine; unplug
 
 recipe offline 'A tarball'
 site=$PWD/site
+# The commands run under the umask 077, which would make this file more private than its manifest.
+touch site/motd
 head -c 10M /dev/urandom >site/firmware
 echo '        - /srv/firmware: { ensure: present, source: firmware }' >>site/manifest.yaml
 follow

@@ -1,5 +1,5 @@
 # A site with secrets comes as a tarball, from a server, and through the agent.
-# Right: the machine decrypts, keeps no clear text, and reads no file outside the archive.
+# Right: the machine decrypts, and keeps no clear text. Only an absolute path of an archive can name a file outside it.
 . "$LIB/repository.sh"
 need busybox
 repository; mkdir www
@@ -13,7 +13,9 @@ kill $!; wait $!; key_is hunter2-wifi
 found=$(grep -rsl hunter2 agent.log /var/{lib,cache}/ccm* /etc/choria /run)
 [ -z "$found" ] || fail "the clear text is in $found"
 
-for path in /case/repo/secrets/gate.age ../../../../../../../../../../../case/repo/secrets/gate.age; do
-    secrets "[$path]"; pack; stable repo/gate.yaml
-    for source in www/site.tgz http://127.0.0.1:8080/{site.tgz,gate.yaml}; do refuses 1 'is outside the files' $source; done
-done
+secrets '[../../../../../../../../../../../case/repo/secrets/gate.age]'; pack; stable repo/gate.yaml
+for source in www/site.tgz http://127.0.0.1:8080/{site.tgz,gate.yaml}; do refuses 1 'is outside the files' $source; done
+
+secrets '[/case/repo/secrets/gate.age]'; pack
+for source in repo/gate.yaml www/site.tgz http://127.0.0.1:8080/site.tgz; do stable $source; done
+refuses 1 'is outside the files' http://127.0.0.1:8080/gate.yaml
