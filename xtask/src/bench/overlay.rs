@@ -221,7 +221,13 @@ fn peer(release: &str) -> Command {
 /// Removes ccm's copy and its state.
 fn forget() -> Outcome {
     let mut remove = Command::new("rm");
-    shell::output(in_folder(remove.args(["-rf", "root", "/var/lib/ccm"]))).map(drop)
+    shell::output(in_folder(remove.args([
+        "-rf",
+        "root",
+        "/var/lib/ccm",
+        "/etc/ccm-state",
+    ])))
+    .map(drop)
 }
 
 fn in_folder(command: &mut Command) -> &mut Command {
@@ -235,7 +241,10 @@ fn folder() -> PathBuf {
 }
 
 const RUNS: usize = 11;
+/// With `/var/lib` in RAM, ccm may keep its state in `/etc`.
 const MOUNT: &str = r#"mount --make-rprivate /
-    for folder in /run /var/lib "$0"; do mount -t tmpfs -o mode=755 none "$folder"; done"#;
+    for folder in /run /var/lib "$0"; do mount -t tmpfs -o mode=755 none "$folder"; done
+    mkdir /run/etc /run/work
+    mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work none /etc"#;
 const PEER: &str =
     r#"mkdir tmp/u; tar xzf "$0.tgz" -C tmp/u; rsync -ac tmp/u/site/overlay/ peer/; rm -r tmp/u"#;
