@@ -244,7 +244,6 @@ const RUNS: usize = 11;
 /// With `/var/lib` in RAM, ccm may keep its state in `/etc`.
 const MOUNT: &str = r#"mount --make-rprivate /
     for folder in /run /var/lib "$0"; do mount -t tmpfs -o mode=755 none "$folder"; done
-    mkdir /run/etc /run/work
-    mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/work none /etc"#;
+    cp -a /etc /run/etc; mount --bind /run/etc /etc"#;
 const PEER: &str =
     r#"mkdir tmp/u; tar xzf "$0.tgz" -C tmp/u; rsync -ac tmp/u/site/overlay/ peer/; rm -r tmp/u"#;
