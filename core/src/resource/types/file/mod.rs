@@ -145,7 +145,7 @@ properties! {
     /// | existing directory | sticky | the source's mode |
     /// | existing directory, not sticky | private, with an entry that is not | closed like the source |
     /// | existing directory | any other | unchanged |
-    /// | world-readable file | closed to others, but not private | the copy fails, since nothing tells a key from /etc/hosts |
+    /// | world-readable file | closed to others, but not private | the copy fails, since ccm cannot know whether the file is secret |
     /// | any other existing file | any | as a new one, but the group and others gain no write permission |
     ///
     /// A copy never opens a path that is closed to other users. It refuses to close one of the
