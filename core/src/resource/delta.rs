@@ -25,7 +25,7 @@ pub struct Delta {
     details: Option<Box<DeltaDetails>>,
 }
 
-/// What is known of a [`Delta`] besides its name.
+/// The old and new value of a [`Delta`], and its causes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeltaDetails {
     /// The old value, if it is known and not a secret.

@@ -22,7 +22,7 @@
 //!
 //! - [`path`] cleans and joins paths; [`address`] distinguishes paths from URLs
 //! - `folder` keeps a manifest's relative paths inside its archive, and [`site_links`] its symlinks
-//! - [`modes`] tells a private file of a site from one that a umask has closed
+//! - [`modes`] decides whether a file of a site is private, or only has a strict umask
 //! - `walk` resolves a path one component at a time, while the caller reads the symlinks
 //!
 //! Editing files:

@@ -1,4 +1,4 @@
-//! Tells a mode that the author has chosen from one that the umask of a checkout has given.
+//! Decides whether the author has chosen the mode of a file, or the umask of the checkout has.
 //!
 //! Git stores only the execute permission. The other bits come from a umask, which has shaped the
 //! manifest too. So the files of a site are compared with their manifest, on every road.

@@ -98,7 +98,7 @@ impl Inventory {
     }
 }
 
-/// Warns of a damaged record, and returns the one that replaces it.
+/// Warns that the record is damaged, and returns an empty one.
 pub(super) fn replace_damaged(path: &str, stage: &mut Stage<'_>) -> Record {
     let text = format!(
         "{path} is damaged, so nothing is retired, and a new record begins. The old one goes to \

@@ -1,4 +1,4 @@
-//! Tells the daemon of an init script from other instances of its program.
+//! Distinguishes the daemon of an init script from other instances of its program.
 //!
 //! While a script's pid file is missing, its daemon is searched by name. That search must leave out
 //! the processes that the pid files of other scripts name, as for two `httpd` of BusyBox.

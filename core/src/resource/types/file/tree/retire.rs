@@ -18,7 +18,7 @@ use crate::resource::{Ready, Resource};
 use crate::text::path;
 use crate::value::NameSet;
 
-/// The source of a recorded copy, as far as it tells which files the site has dropped.
+/// The source of a recorded copy, with the parts in which a missing file does not count as dropped.
 pub(crate) struct CopySource {
     /// The `type#name` of the resource.
     pub(crate) id: String,
